@@ -12,7 +12,6 @@ const (
 	slicedWarmup, slicedSteady = Duration(300 * time.Millisecond), Duration(2 * time.Second) // on loopback
 	pointWarmup, pointLength   = Duration(300 * time.Millisecond), Duration(700 * time.Millisecond)
 	levelWarmup, levelLength   = Duration(200 * time.Millisecond), Duration(2 * time.Second) // of a closed loop
-	levelLengthMin             = Duration(500 * time.Millisecond)
 	shortOperations            = 1200
 )
 
@@ -26,7 +25,7 @@ func (s *Scenario) UseShortRuns() bool {
 	case s.Capacity != nil:
 		length := levelLength
 		if s.inShortSlices() { // the levels share that time, so that a budget gets enough rounds for an interval
-			length = max(levelLengthMin, levelLength/Duration(max(1, len(s.Capacity.Clients))))
+			length = max(steadyMin, levelLength/Duration(max(1, len(s.Capacity.Clients))))
 		}
 		s.Warmup = min(s.Warmup, levelWarmup)
 		s.Steady = min(s.Steady, Duration(time.Duration(length).Round(100*time.Millisecond)))

@@ -54,13 +54,11 @@ func (p *FaultPlan) UnmarshalYAML(unmarshal func(any) error) error {
 	return unmarshal((*plain)(p))
 }
 
+// steadyMin is the shortest measured phase.
+const steadyMin = Duration(500 * time.Millisecond)
+
 func (s Scenario) validatePhases(f *fieldErrors) {
 	f.need(s.Warmup >= 0 && s.Warmup <= phaseMax, "warmup", s.Warmup, "0s to %s", phaseMax)
-	steadyMin := Duration(time.Second)
-	if s.Capacity != nil {
-		steadyMin = levelLengthMin
-	}
-
 	f.need(s.Steady >= steadyMin && s.Steady <= phaseMax, "steady", s.Steady, "%s to %s", steadyMin, phaseMax)
 	f.need(s.Trial.Settle >= 0 && s.Trial.Settle <= phaseMax, "trial.settle", s.Trial.Settle, "0s to %s", phaseMax)
 	f.need(s.Trial.Watch >= 0 && s.Trial.Watch <= phaseMax, "trial.watch", s.Trial.Watch, "0s to %s", phaseMax)

@@ -21,6 +21,9 @@ func TestLatencyKeepsLongerRoundsForARateOrAThreshold(t *testing.T) {
 		Shorten(&s)
 		Size(&s, Host{}, func(flag string) bool { return flag == given })
 
+		if err := s.Validate(); err != nil {
+			t.Errorf("given %q: %v", given, err)
+		}
 		if got := fmt.Sprintf("%d of %s after %s", s.Runs, s.Steady, s.Warmup); got != want || s.Interleave != "slices" {
 			t.Errorf("given %q: got rounds %s in %s, want %s in slices", given, got, s.Interleave, want)
 		}
