@@ -152,7 +152,11 @@ func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (tim
 
 	s := hostwatch.Span{From: began + lead, To: l.Clock.Now()}
 	tolerance := func() time.Duration { return lead + (s.Length()-length)/backlogGrowth }
+	planned := s.To
 	for s.Length() < length+backlogMax && ctx.Err() == nil && l.backlog(ctx, s.To, tolerance()) {
+		s.To = l.Clock.Now()
+	}
+	if s.To > planned { // the backlog was served during the last wait, and must count for the achieved rate
 		s.To = l.Clock.Now()
 	}
 

@@ -63,4 +63,11 @@ func TestBacklogExtendsSlice(t *testing.T) {
 		t.Errorf("got a slice of %v with %v, want at least 250 operations, and one that waited for most of the stall",
 			took, stats)
 	}
+
+	// Otherwise, a stall in the last slice would look like overload.
+	for e := range l.trace.Between(l.slices[0].From, l.slices[0].From+100*ms) {
+		if e.Done > l.slices[0].To {
+			t.Fatalf("the stalled operation %d ended at %v, after its slice %v", e.Seq, e.Done, l.slices[0])
+		}
+	}
 }
