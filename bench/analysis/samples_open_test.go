@@ -8,7 +8,7 @@ import (
 )
 
 func TestSendLagInOneProcessLeavesTheLowerPercentilesExact(t *testing.T) {
-	for inflated, want := range map[string]string{"p90": result.Exact, "p50": result.AtMost, "": result.AtMost} {
+	for inflated, want := range map[string]result.Limit{"p90": result.Exact, "p50": result.AtMost, "": result.AtMost} {
 		run := []result.OpenPoint{
 			{OfferedPerS: 1000, AchievedPerS: 1000, P50Us: 11e3, P99Us: 20e3, N: 400, Runs: 1, Inflated: inflated},
 		}
