@@ -19,7 +19,8 @@ func TestSendLagInOneProcessLeavesTheLowerPercentilesExact(t *testing.T) {
 		p50, _ := values.Value(metric.ResponseP50, FixedRate)
 		p99, _ := values.Value(metric.ResponseP99, FixedRate)
 		if p50.Bound != want || p99.Bound != result.AtMost {
-			t.Errorf("inflated from %q: got the bounds %q and %q, want %q and an upper one", inflated, p50.Bound, p99.Bound, want)
+			t.Errorf("inflated from %q: got the bounds %q and %q, want %q and an upper one",
+				inflated, p50.Bound, p99.Bound, want)
 		}
 	}
 }

@@ -26,7 +26,12 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 		summary result.Summary
 		want    string
 	}{
-		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: conclusiveEstimate}}}, ""},
+		{result.Summary{
+			Effects: []result.Effect{{Metric: "response.p50", Estimate: conclusiveEstimate}},
+			Best:    []result.Best{{Metric: "response.p50"}},
+		}, ""},
+		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: conclusiveEstimate}}}, // unconfirmed
+			"some comparisons inconclusive; to measure until decided"},
 		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: inconclusiveEstimate}}},
 			"some comparisons inconclusive; to measure until decided"},
 		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: conclusiveEstimate}}}}, ""},

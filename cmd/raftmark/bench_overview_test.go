@@ -99,7 +99,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 6 parts, expected duration 3m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 6 parts, expected duration 4m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
 	wantRun(t, 2, "-L nodes=3,5: must have one value, because the overview already compares log", "bench", "overview",

@@ -83,8 +83,8 @@ func TestTrialsTakeTurnsWhereClustersCanBePaused(t *testing.T) {
 	}{
 		{"standard", "index", "slices [{leader-kill 6} {leader-pause 6}]", nil},
 		{"standard", "lease", "rounds [{leader-kill 6} {leader-pause 6}]", nil},
-		{"failover-loaded", "index", "slices [{leader-pause 4}]", nil},
-		{"failover-loaded", "index", " [{leader-kill 4}]", []string{applies.Service}},
+		{"failover-loaded", "index", "slices [{leader-pause 3}]", nil},
+		{"failover-loaded", "index", " [{leader-kill 3}]", []string{applies.Service}},
 	} {
 		s, _, err := bench.LoadScenarioWith(c.name, nil)
 		if err != nil {

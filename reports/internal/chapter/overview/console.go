@@ -13,7 +13,7 @@ import (
 
 // opening renders the title, the lead and the numbers of the first screen around its tables.
 func opening(d page.Document, tables string) string {
-	return format.Wrap("", d.Title+".", d.Lead) + tables + layout.NumberLines(d.Numbers)
+	return format.Wrap("", sentences(d.Title+".", d.Lead)) + tables + layout.NumberLines(d.Numbers)
 }
 
 // compact renders the first screen as plain text.

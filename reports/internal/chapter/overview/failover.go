@@ -18,7 +18,7 @@ func outageKey() analysis.Key { return analysis.Key{Name: metric.Outage, At: fau
 // outage describes the outage under a light load, after a crash and after a pause of the leader.
 func (p Part) outage() content {
 	c := content{metrics: []analysis.Key{outageKey()}, load: p.offered()}
-	c.rows = []row{{p, outageKey(), "leader-kill outage", "Leader failures " + c.load + "."}}
+	c.rows = []row{{p, outageKey(), "leader-kill outage", "Failures " + c.load + "."}}
 	c.charts = []page.Block{bars{
 		id:    "outages",
 		title: "Outage after a leader kill",
@@ -70,7 +70,11 @@ func faultNoun(kind string) string { return strings.TrimPrefix(kind, "leader-") 
 func (p Part) loadedOutage() content {
 	key := analysis.Key{Name: metric.Outage, At: p.mainFault()}
 	c := content{metrics: []analysis.Key{key}, load: p.offered(), charts: p.aroundFault()}
-	c.rows = []row{{p, key, "outage, heavy load", "Heavy load: a leader " + faultNoun(key.At) + " " + c.load + "."}}
+	note := "Heavy load " + c.load
+	if key.At == faultkind.LeaderPause {
+		note += ", with a paused leader"
+	}
+	c.rows = []row{{p, key, "outage, heavy load", note + "."}}
 
 	times := each(p.Arms, func(a *model.Arm) string {
 		if r := faults.RecoveryOf(p.Study, a, key.At); r.Trials > 0 && r.Unrecovered == 0 {

@@ -43,9 +43,8 @@ func New(parts []Part, x overview.Index) Report {
 		r.addSystemTerms(parts)
 	default:
 		s, single := newSummary(rows).withoutSingleArms()
-		lines = append(single, lines...)
-		r.addFirstScreen(s, lines, named[overview.Latency])
-		tables = s.text() + layout.NumberLines(lines) + r.addErrors(parts)
+		r.addFirstScreen(s, slices.Concat(single, lines), named[overview.Latency])
+		tables = s.text() + layout.NumberLines(single) + r.addErrors(parts) // one screen has no room for the other lines
 		r.addSystemTerms(parts)
 	}
 	r.Description = x.Description

@@ -24,6 +24,12 @@ func (s summary) stallRow() int {
 	})
 }
 
+// hasStalls reports whether the table counts any stall.
+func (s summary) hasStalls() bool {
+	i := s.stallRow()
+	return i >= 0 && slices.ContainsFunc(s.rows[i].Arms, func(a *model.Arm) bool { return a.Steady.Stalls > 0 })
+}
+
 // addStalls extends the row's label and its value in each column.
 func (r row) addStalls(cells []table.Cell, columns []string) {
 	cells[0].Text += stallsLabel

@@ -130,7 +130,7 @@ func (r row) ratio(x pair) (ratio result.Ratio, unranked string, ok bool) {
 
 // table returns the table, which is empty if no part is valid.
 func (s summary) table() *table.Table {
-	t := format.Table(s.caption(), 1, append([]string{"metric"}, s.columns...)...)
+	t := format.Table(s.caption(s.stallRow() >= 0), 1, append([]string{"metric"}, s.columns...)...)
 	pairs := slices.DeleteFunc(slices.Clone(s.pairs), func(x pair) bool {
 		return !slices.ContainsFunc(s.rows, func(r row) bool { return !r.ratioCell(x).Blank })
 	})
@@ -219,7 +219,7 @@ func (r row) ratioCell(x pair) table.Cell {
 }
 
 // caption states the loads, what the numbers are, and why some ratios do not rank their arms.
-func (s summary) caption() string {
+func (s summary) caption(defineStall bool) string {
 	const means = "Geometric means of runs or trials."
 
 	var notes, reasons []string
@@ -250,7 +250,7 @@ func (s summary) caption() string {
 	}
 
 	notes = append(notes, s.notes...)
-	if s.stallRow() >= 0 {
+	if defineStall {
 		notes = append(notes, stallsNote())
 	}
 	notes = append(notes, legend, marks.String())
@@ -280,7 +280,7 @@ func (s summary) text() string {
 				ratios.Add(append([]table.Cell{name}, cells[first:]...)...)
 			}
 		}
-		text = values.Fit(indent, format.ConsoleWidth) + "\n" + ratios.Fit(indent, format.ConsoleWidth)
+		text = values.Fit(indent, format.ConsoleWidth) + ratios.Fit(indent, format.ConsoleWidth)
 	}
-	return "\n" + format.Unruled(text) + "\n" + format.Wrap("", t.Caption)
+	return "\n" + format.Unruled(text) + format.Wrap("", s.caption(s.hasStalls()))
 }

@@ -40,7 +40,7 @@ func TestTableHasEachFailureAndTailOfEveryTransport(t *testing.T) {
 		reporttest.Contains(t, cell(t, r, c.row, c.column), c.want)
 	}
 
-	reporttest.Contains(t, compactOf(r), "Heavy load: a leader pause at")
+	reporttest.Contains(t, compactOf(r), "ops/s, with a paused leader.", "In a stall")
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "Throughput around a leader pause")
 }
 
@@ -50,6 +50,6 @@ func TestBatchingAndPipeliningAreEachComparedWithTheDefault(t *testing.T) {
 	r, _ := renderOverview(t, reporttest.Overview{})
 	reporttest.Contains(t, unwrapped(r), "With a 10 ms round trip, batching shows no clear effect; pipelining raises "+
 		"the throughput by 4", "and cuts the p50 latency by 31%", "without pipelining 1,7")
-	reporttest.Contains(t, compactOf(r), "What batching buys throughput × 1.0", "What pipelining buys throughput × 1.4",
-		"p50 latency × 0.69")
+	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "What batching buys: throughput × **1.0",
+		"What pipelining buys: throughput × **1.4", "p50 latency × **0.69")
 }
