@@ -69,7 +69,7 @@ func TestAddingAResultRepairsStalePages(t *testing.T) {
 	must(t, os.Remove(filepath.Join(dir, digestOfA)))
 	edit(t, filepath.Join(dir, "b/report/digest.jsonl"), `"value":"`, `"value":"9`)
 	must(t, os.Remove(filepath.Join(dir, "c/report/index.html")))
-	edit(t, filepath.Join(dir, "d/report/digest.jsonl"), "raftmark.digest/3", "raftmark.digest/0")
+	edit(t, filepath.Join(dir, "d/report/digest.jsonl"), "raftmark.digest/4", "raftmark.digest/0")
 
 	publish(t, dir, site.Options{}, results[4])
 	wantSameAsFreshSite(t, dir, results...)
@@ -81,7 +81,7 @@ func TestSiteOfALaterReleaseIsRefusedUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	results := writeResultSeries(t, 2)
 	publish(t, dir, site.Options{}, results[0])
-	edit(t, filepath.Join(dir, digestOfA), "raftmark.digest/3", "raftmark.digest/99")
+	edit(t, filepath.Join(dir, digestOfA), "raftmark.digest/4", "raftmark.digest/99")
 	before := contents(t, dir)
 
 	_, err := site.Publish(t.Context(), dir, results[1:], site.Options{})
