@@ -16,8 +16,8 @@ func TestSendLagInOneProcessLeavesTheLowerPercentilesExact(t *testing.T) {
 		arm.Open = result.OpenMedians(arm.OpenRuns)
 
 		values := TabulateValues(resultOf(arm)).Arms[0]
-		p50, _ := values.Value(metric.ResponseP50, FixedRate)
-		p99, _ := values.Value(metric.ResponseP99, FixedRate)
+		p50, _ := values.ValueOrDetail(metric.ResponseP50, FixedRate)
+		p99, _ := values.ValueOrDetail(metric.ResponseP99, FixedRate)
 		if p50.Bound != want || p99.Bound != result.AtMost {
 			t.Errorf("inflated from %q: got the bounds %q and %q, want %q and an upper one",
 				inflated, p50.Bound, p99.Bound, want)
