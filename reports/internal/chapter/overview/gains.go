@@ -111,7 +111,8 @@ func (g gains) lines() (all []page.Number) {
 	for _, f := range g.features {
 		factors := format.DistinctOf(g.metrics, func(key analysis.Key) string {
 			if ratio, ok := g.ratio(f.without, key); ok {
-				return gainLabel(key) + " × *" + format.Ratio(ratio.Estimate) + "*"
+				factor, interval, _ := strings.Cut(format.Ratio(ratio.Estimate), " ")
+				return gainLabel(key) + " × *" + factor + "* " + interval
 			}
 			return ""
 		})
